@@ -214,7 +214,7 @@ export const Member = Type.Object({
       ),
       digestEqual: nullable(Type.Boolean(), {
         description:
-          "Whether the member's last digest equals this node's digest; null if the member has not sent a digest, or is not alive. Short differences are normal under load.",
+          "Whether the member's last digest equals this node's digest; null if that is unknown, for example because the member does not answer. False during a backlog of changes. Short differences are normal under load.",
       }),
       clockOffsetMs: unlessUnknown(
         "Milliseconds by which the member's wall clock is ahead of this node's clock; null if unknown.",

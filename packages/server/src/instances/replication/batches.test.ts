@@ -112,6 +112,52 @@ test.for([
   expect(receiver.replicator.isCatchingUp).toBe(false)
 })
 
+/** Returns what a node reports about `n2`. */
+function statusOfSecond({ replicator }: TestNode) {
+  return new ClusterStatusView(replicator).members()[1] ?? expect.unreachable()
+}
+
+test.for([
+  { changes: 'one instance', idOf: () => 'hot' },
+  { changes: 'new instances', idOf: (step: number) => `i${step}` },
+])('the lag stays near the round trip under steady changes of $changes', ({ idOf }) => {
+  const { start, run, links } = testNodes()
+  const [sender] = NAMES.map((name) => start(name, NAMES)) as [TestNode]
+  run(BOOT_MS)
+  links.slow('n1', 'n2', 200)
+  for (let step = 0; step < 1_000; step += 1) {
+    sender.register(idOf(step), `${step}`)
+    run(20)
+  }
+  expect(statusOfSecond(sender).lag).toBeGreaterThanOrEqual(200)
+  expect(statusOfSecond(sender).lag).toBeLessThan(500)
+})
+
+test('the lag grows while a burst waits, although batches and heartbeats are acknowledged', () => {
+  const { start, run, throttle } = testNodes()
+  const [sender] = NAMES.map((name) => start(name, NAMES)) as [TestNode]
+  run(BOOT_MS)
+  throttle('n1', 'n2', 100)
+  for (let at = 0; at < 400; at += 1) registerWith(sender, `i${at}`, 'v'.repeat(5_000))
+  run(10_000)
+  expect(statusOfSecond(sender).lag).toBe(10_000)
+})
+
+test('does not report a peer as in sync that sends heartbeats, but acknowledges nothing', () => {
+  const { start, run, links } = testNodes()
+  const [sender, deaf] = NAMES.map((name) => start(name, NAMES)) as [TestNode, TestNode]
+  run(BOOT_MS)
+  expect(statusOfSecond(sender)).toMatchObject({ state: 'alive', digestEqual: true })
+  for (const from of NAMES) links.cut(from, 'n2')
+  sender.register('a')
+  run(6_000)
+  expect(deaf.ids()).toEqual([])
+  expect(statusOfSecond(sender)).toMatchObject({ state: 'alive', digestEqual: undefined })
+  const link = sender.replicator.routes.links.get('n2') ?? expect.unreachable()
+  link.digestEqual = false
+  expect(statusOfSecond(sender).digestEqual).toBe(false)
+})
+
 test('bursts that a fast link delivers at once are no backlog', () => {
   const { start, run } = testNodes()
   const [sender, receiver] = NAMES.map((name) => start(name, NAMES)) as [TestNode, TestNode]

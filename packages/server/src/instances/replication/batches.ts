@@ -141,6 +141,10 @@ export class Batches {
     // Only the acknowledgement of a direct batch proves that the direct route works.
     if (sent.via === link.node) link.ackedAtMs = nowMs
     if (link.outbox.size === 0) link.waitingSinceMs = UNKNOWN
+    else if (sent.entries.length > 0 && !sent.isFull) {
+      // That batch had room for all earlier changes. Under steady writes, the queue is never empty.
+      link.waitingSinceMs = Math.max(link.waitingSinceMs, sent.atMs)
+    }
     this.#options.core.options.metrics.peerRecordsSent.inc(sent.entries.length)
     this.#options.rejoinLog.sent(link.node, sent.entries)
     sent.entries.forEach((entry, at) => {

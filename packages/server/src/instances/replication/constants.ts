@@ -83,8 +83,8 @@ export const BATCHES_IN_FLIGHT_MAX = 4
 export const QUEUEING_MS = 1_000
 
 /**
- * A node has a backlog for a peer when its batches have been full for this long. A burst that a
- * fast route delivers sooner must not count, since a backlog keeps dead instances visible.
+ * A node has a backlog for a peer when its batches have been full for this long. On a fast route, the
+ * small first batches of a burst are full too, and a backlog keeps dead instances visible.
  */
 export const BACKLOG_AFTER_MS = 1_000
 

@@ -34,7 +34,7 @@ interface Waiting {
 export interface BatchRoute {
   /** The node that it is sent to first. */
   readonly via: string
-  /** True if the receiver recognizes a backlog only by batches of the maximum size. */
+  /** True if the receiver recognizes a backlog only by batches of `BATCH_RECORDS_MAX` records. */
   readonly needsFullBatches: boolean
   /**
    * False if nothing arrives from the receiver. Missing acknowledgements then say nothing about the
@@ -50,7 +50,7 @@ export interface NextBatch {
   readonly records: readonly ShippedRecord[]
   /** The approximate size of the records. */
   readonly bytes: number
-  /** True when the queue may contain more entries. */
+  /** True when it has reached its limit of records or bytes, so the queue may contain more. */
   readonly isFull: boolean
 }
 
@@ -61,6 +61,7 @@ export interface SentBatch {
   /** True for each record of which only the life was sent. */
   readonly lifeOnly: readonly boolean[]
   readonly bytes: number
+  readonly isFull: boolean
   /** The bytes in flight on its route when it had been sent, including its own. */
   readonly loadBytes: number
   readonly atMs: number
@@ -178,11 +179,15 @@ export class Outbox {
   }
 
   /** Records that a batch was sent with the current state of these entries. */
-  sent(seq: number, { entries, bytes }: NextBatch, how: Pick<SentBatch, 'atMs' | 'via'>): void {
+  sent(
+    seq: number,
+    { entries, bytes, isFull }: NextBatch,
+    how: Pick<SentBatch, 'atMs' | 'via'>,
+  ): void {
     const records = entries.map(({ record }) => record)
     const lifeOnly = entries.map((entry) => this.#waiting.get(entry)?.lifeOnly === true)
     const loadBytes = bytesOf(this.#awaited(how.via, how.atMs)) + bytes
-    this.#inFlight.set(seq, { entries, records, lifeOnly, bytes, loadBytes, ...how })
+    this.#inFlight.set(seq, { entries, records, lifeOnly, bytes, isFull, loadBytes, ...how })
     for (const entry of entries) {
       const waiting = this.#waiting.get(entry)
       if (!waiting) continue

@@ -22,7 +22,7 @@ export class PeerLink {
   heardAckAtMs: number
   /** Plane time at which the last batch was sent. */
   batchedAtMs = UNKNOWN
-  /** Plane time since which changes are queued; unknown while the queue is empty. */
+  /** Plane time since which the queued changes have waited at most; unknown while the queue is empty. */
   waitingSinceMs = UNKNOWN
   /** The nodes that the peer reaches directly, from its last message. */
   direct: ReadonlySet<string> = new Set()
@@ -81,9 +81,9 @@ export class PeerLink {
 
   /** Whether the peer has the same records, as far as this node knows. */
   isInSync(nowMs: number): boolean | undefined {
-    // Digests are not compared during a backlog, so the last result is outdated.
-    const isBehind = this.backlogSinceMs !== UNKNOWN || this.outbox.hasBacklog(nowMs)
-    return isBehind ? false : this.digestEqual
+    // An earlier match is outdated while changes wait in a backlog, or go unacknowledged.
+    if (this.backlogSinceMs !== UNKNOWN || this.outbox.hasBacklog(nowMs)) return false
+    return this.digestEqual === true && this.isSilent(nowMs) ? undefined : this.digestEqual
   }
 
   /** True when the peer has not acknowledged anything for `LOST_MS`. */

@@ -49,8 +49,7 @@ export interface MemberStatus {
    */
   readonly lag: number
   /**
-   * Whether the member's digest equals this node's. Undefined if the member has not sent a digest,
-   * or is not alive. False during a backlog in either direction.
+   * See `PeerLink.isInSync`. Undefined for a member that is not alive.
    */
   readonly digestEqual: boolean | undefined
   /** The member's wall clock minus this node's wall clock. */
