@@ -146,6 +146,9 @@ test('changes that wait are one finding for each receiver, unless a port explain
   expect(late(12_000).block('n1,n2>n3', 'http').conclude().risks).toHaveLength(1)
   expect(late(12_000).block('n1>n2', 'http').conclude().risks).toHaveLength(2)
   expect(late(12_000).miss('n3', 'n1', 'n2').conclude().risks).toHaveLength(1)
+  const restarted = late(600_000)
+  restarted.at('n3').upMs = 5_000
+  expect(restarted.conclude().risks).toEqual([])
 })
 
 test('missing heartbeats are a note while a node has only just started', () => {

@@ -103,10 +103,13 @@ export function stalledReplicationCauses(broken: readonly Link[], facts: Cluster
     const forMs = Math.max(...ids.map((id) => facts.bothUpMs(by, id)))
     return onceLasting({ check: 'peers', message }, forMs, START_GRACE_MS)
   })
+  // The lag of a node that has just restarted includes the time for which it was down.
   const late = groupsBy(
     open.filter(
       ({ state, lagMs, by, id }) =>
-        state === 'heard' && lagMs > LAG_MAX_MS && !facts.misses(id, by),
+        state === 'heard' &&
+        Math.min(lagMs, facts.bothUpMs(by, id)) > LAG_MAX_MS &&
+        !facts.misses(id, by),
     ),
     ({ id }) => id,
   ).map((sightings): Cause => {

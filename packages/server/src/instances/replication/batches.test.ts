@@ -143,19 +143,46 @@ test('the lag grows while a burst waits, although batches and heartbeats are ack
   expect(statusOfSecond(sender).lag).toBe(10_000)
 })
 
-test('does not report a peer as in sync that sends heartbeats, but acknowledges nothing', () => {
+test('reports the lag of a peer that receives nothing, and no match until it has the changes', () => {
   const { start, run, links } = testNodes()
   const [sender, deaf] = NAMES.map((name) => start(name, NAMES)) as [TestNode, TestNode]
   run(BOOT_MS)
   expect(statusOfSecond(sender)).toMatchObject({ state: 'alive', digestEqual: true })
   for (const from of NAMES) links.cut(from, 'n2')
   sender.register('a')
-  run(6_000)
-  expect(deaf.ids()).toEqual([])
-  expect(statusOfSecond(sender)).toMatchObject({ state: 'alive', digestEqual: undefined })
-  const link = sender.replicator.routes.links.get('n2') ?? expect.unreachable()
-  link.digestEqual = false
-  expect(statusOfSecond(sender).digestEqual).toBe(false)
+  run(2 * BEAT_MS)
+  expect(statusOfSecond(sender).digestEqual).toBeUndefined()
+
+  sender.replicator.disconnected('n2.test:7400', 'n2')
+  run(28_000)
+  expect(statusOfSecond(sender)).toMatchObject({
+    state: 'alive',
+    outbox: 0,
+    lag: 30_000,
+    digestEqual: false,
+  })
+
+  links.healAll()
+  for (let step = 0; step < 1_000; step += 1) {
+    run(10)
+    expect(statusOfSecond(sender).digestEqual === true && deaf.ids().length === 0).toBe(false)
+  }
+  expect(statusOfSecond(sender)).toMatchObject({ lag: 0, digestEqual: true })
+})
+
+test('neither node reports a match before the last record of a backlog has arrived', () => {
+  const { start, run, throttle } = testNodes()
+  const [sender, receiver] = NAMES.map((name) => start(name, NAMES)) as [TestNode, TestNode]
+  run(BOOT_MS)
+  for (const to of NAMES) throttle('n1', to, 60)
+  for (let at = 0; at < 100; at += 1) registerWith(sender, `i${at}`, 'v'.repeat(7_500))
+  run(5_000)
+  const reports = new Set<boolean | undefined>()
+  for (; receiver.ids().length < 100; run(100)) {
+    reports.add(statusOfSecond(sender).digestEqual)
+    reports.add(new ClusterStatusView(receiver.replicator).members()[0]?.digestEqual)
+  }
+  expect(reports).toEqual(new Set([false, undefined]))
 })
 
 test('bursts that a fast link delivers at once are no backlog', () => {

@@ -107,6 +107,7 @@ export class Batches {
     const { core, routes } = this.#options
     for (const link of routes.links.values()) {
       if (link.isSilent(nowMs)) link.giveUp()
+      if (link.waitedMs(nowMs) >= BEAT_MS) link.forgetMatch()
       this.#flush(link, nowMs, true)
     }
     const own = memberEntry(core, core.options.node)
@@ -142,7 +143,8 @@ export class Batches {
     if (sent.via === link.node) link.ackedAtMs = nowMs
     if (link.outbox.size === 0) link.waitingSinceMs = UNKNOWN
     else if (sent.entries.length > 0 && !sent.isFull) {
-      // That batch had room for all earlier changes. Under steady writes, the queue is never empty.
+      // All earlier changes were sent with that batch or before it. Under steady writes, the queue
+      // is never empty.
       link.waitingSinceMs = Math.max(link.waitingSinceMs, sent.atMs)
     }
     this.#options.core.options.metrics.peerRecordsSent.inc(sent.entries.length)

@@ -145,6 +145,7 @@ export class Inbox {
     core.leading.hear(message.wallMs)
     if (message.hasBacklog !== true) link.backlogSinceMs = UNKNOWN
     else if (link.backlogSinceMs === UNKNOWN) link.backlogSinceMs = nowMs
+    if (message.hasBacklog === true) link.forgetMatch()
     // The digest of an overtaken batch may lack the changes of the batch that overtook it.
     const isOvertaken = message.seq < link.heardSeq
     link.heardSeq = message.seq

@@ -22,7 +22,10 @@ export class PeerLink {
   heardAckAtMs: number
   /** Plane time at which the last batch was sent. */
   batchedAtMs = UNKNOWN
-  /** Plane time since which the queued changes have waited at most; unknown while the queue is empty. */
+  /**
+   * Plane time since which the unacknowledged changes have waited at most, including those that
+   * were dropped while the peer is silent. Unknown if there are none.
+   */
   waitingSinceMs = UNKNOWN
   /** The nodes that the peer reaches directly, from its last message. */
   direct: ReadonlySet<string> = new Set()
@@ -74,16 +77,23 @@ export class PeerLink {
    */
   giveUp(): void {
     this.needsSync = true
-    if (this.connected) return
-    this.outbox.clear()
-    this.waitingSinceMs = UNKNOWN
+    if (!this.connected) this.outbox.clear()
   }
 
-  /** Whether the peer has the same records, as far as this node knows. */
+  /** How long the oldest unacknowledged change has waited at most; 0 without one. */
+  waitedMs(nowMs: number): number {
+    return this.waitingSinceMs === UNKNOWN ? 0 : nowMs - this.waitingSinceMs
+  }
+
+  /** Whether the peer has the same records; undefined if this node does not know. */
   isInSync(nowMs: number): boolean | undefined {
-    // An earlier match is outdated while changes wait in a backlog, or go unacknowledged.
-    if (this.backlogSinceMs !== UNKNOWN || this.outbox.hasBacklog(nowMs)) return false
-    return this.digestEqual === true && this.isSilent(nowMs) ? undefined : this.digestEqual
+    const isBehind = this.backlogSinceMs !== UNKNOWN || this.outbox.hasBacklog(nowMs)
+    return isBehind ? false : this.digestEqual
+  }
+
+  /** Forgets that the digests were equal, because changes are late in either direction. */
+  forgetMatch(): void {
+    if (this.digestEqual === true) this.digestEqual = undefined
   }
 
   /** True when the peer has not acknowledged anything for `LOST_MS`. */

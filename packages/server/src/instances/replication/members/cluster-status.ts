@@ -5,7 +5,6 @@
  */
 
 import { RegistryError, type ZoneView } from '@rollcall/protocol'
-import { UNKNOWN } from '../../constants.ts'
 import { isLive } from '../../record/record.ts'
 import { HEX, LANE_DIGITS } from '../constants.ts'
 import { hasOtherMembers, membersSeen, type Scheme } from './membership.ts'
@@ -96,7 +95,7 @@ export class ClusterStatusView {
       const isAlive = self || heard.isAlive(member.node, nowMs)
       const isMember = isLive(member.entry.record)
       const isLost = isMember && !isAlive
-      const waitedMs = link && link.waitingSinceMs !== UNKNOWN ? nowMs - link.waitingSinceMs : 0
+      const waitedMs = link?.waitedMs(nowMs) ?? 0
       return {
         id: member.node,
         address: self ? address : member.address,
