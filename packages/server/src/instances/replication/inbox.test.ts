@@ -78,3 +78,10 @@ test("a peer's backlog begins with its first report, and ends with a batch witho
   deliver()
   expect(link.backlogSinceMs).toBe(UNKNOWN)
 })
+
+test("an earlier match does not return at the end of a peer's backlog", () => {
+  const { replicator, link, deliver } = setUp()
+  deliver({ hasBacklog: true })
+  deliver({ records: recordsOf(1) })
+  expect(link.isInSync(replicator.core.time.lastMs)).toBeUndefined()
+})
