@@ -210,7 +210,7 @@ export const Member = Type.Object({
       ),
       outbox: Field.Integer('Number of records that are still to be sent to the member.'),
       lag: Field.Integer(
-        'Age of the oldest record in `outbox`, in milliseconds; 0 if there are none. For a lost node: the time since its last heartbeat.',
+        'Age of the oldest unacknowledged change, in milliseconds; 0 if there are none. For a lost node: the time since its last heartbeat.',
       ),
       digestEqual: nullable(Type.Boolean(), {
         description:

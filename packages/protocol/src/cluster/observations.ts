@@ -40,7 +40,7 @@ export const ObservedPeer = Type.Object({
   }),
   http: Type.Optional(LinkState),
   raft: Type.Optional(LinkState),
-  lagMs: Field.Integer('The age of the oldest change that waits to be sent to the peer.'),
+  lagMs: Field.Integer('The age of the oldest change that the peer has not acknowledged.'),
   differsForMs: Optional.Integer("For how long the peer's instances have differed."),
   clockOffsetMs: Optional.Integer("How far the peer's clock is ahead."),
 })

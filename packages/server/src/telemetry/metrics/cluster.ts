@@ -50,7 +50,7 @@ export const CLUSTER_METRICS = {
   peerLag: labelledGauge({
     name: 'rollcall_peer_lag_seconds',
     label: 'peer',
-    help: 'Age of the oldest record that is queued for the peer. For a lost peer, the time since its last heartbeat.',
+    help: 'Age of the oldest change that the peer has not acknowledged. For a lost peer, the time since its last heartbeat.',
   }),
   peerSilence: labelledGauge({
     name: 'rollcall_peer_silence_seconds',
