@@ -33,10 +33,10 @@ const ZONE_HEADINGS = ['ZONE', 'STATE', 'DELAY', 'INSTANCES', 'SERVICES', 'VIA',
 
 const COLUMNS = `
 UNSENT counts the instance changes that are waiting to be sent to the listed node, and DELAY is the
-age of the oldest change. IN SYNC says whether that node has the same instances as the node that
-answers; a brief "no" is normal under load. CLOCK OFFSET is how far its clock is ahead. CATALOG is
-its role in storing keys and namespaces: the leader orders all writes, a follower has a copy and a
-vote, and a learner is still catching up.`
+age of the oldest change that it has not acknowledged. IN SYNC says whether that node has the same
+instances as the node that answers; a brief "no" is normal under load. CLOCK OFFSET is how far its
+clock is ahead. CATALOG is its role in storing keys and namespaces: the leader orders all writes, a
+follower has a copy and a vote, and a learner is still catching up.`
 
 const SEPARATE =
   'Each node has its own keys and leases. Start the nodes with --raft and --join to share one catalog.'
