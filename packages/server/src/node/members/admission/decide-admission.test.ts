@@ -12,6 +12,8 @@ const SINGLE = { own: { members: ['n1'] }, remembered: [], join: ['n1:1', 'm1:1'
 const younger = { identity: { token: 'young', foundedAtMs: 3_000 } }
 const DETACH = '"rollcall members detach --data /data"'
 const west = { zone: 'west' }
+const namesake = (more: Partial<NodeReport> = {}) =>
+  theirs('n1', { address: 'west:1', ...west, member: original().member, ...more })
 const alone = (node: string) => theirs(node, { members: [node] })
 const RECOVERED = { own: { members: ['n1'], data: { recoveredAtMs: 5 } } }
 const recoveredAt = (at: number) => ({ member: member('running', { recoveredAt: at }) })
@@ -30,6 +32,7 @@ test.each<[string, NodeReport[], Situation]>([
   [DETACH, [original()], { own: { id: 'renamed' } }],
   ['is a copy of', [original(west), ours('n2', west), ours('n3', west)], {}],
   ['is a copy of', [original(), ours('n2'), ours('n3')], RECOVERED],
+  ['is a copy of', [original({ identity: undefined })], {}],
   [`for staging, run ${DETACH}`, [ours('n1')], {}],
   ['use an empty folder', [ours('n1')], { own: { data: undefined }, member: undefined }],
   ['which --join names', [alone('m1')], SINGLE],
@@ -81,6 +84,8 @@ test.each<[string, NodeReport[], Situation]>([
   ['it is the first node that moves', [ours('n2'), ours('n3')], { join: ['a:1', 'b:1'] }],
   ['neither node has a member', [ours('n4', { member: undefined })], { member: undefined }],
   ['a linked zone uses its id', [theirs('n1', west)], { join: [], peers: ['n1:1'] }],
+  ['a linked zone uses its member id', [ours('n2'), namesake()], { peers: ['west:1'] }],
+  ['an unlisted cluster uses its member id', [namesake({ zone: 'east' })], {}],
   ['an unlisted cluster uses its id', [theirs('n1', { address: 'n2:1' })], { join: [] }],
   ['two single nodes have met before', [alone('m1')], { ...SINGLE, remembered: ['m1:1'] }],
   ['it does not know its members', [alone('m1')], { ...SINGLE, own: { members: [] } }],
@@ -118,6 +123,7 @@ test.each<[string, string | undefined, NodeReport, Situation]>([
   ['its original, which has started first', 'refuse', original(), { hasMajority: true }],
   ['a copy that has started later', 'avoid', original(later), { hasMajority: true }],
   ['a copy without a majority', 'avoid', original({ hasLeader: false }), { hasMajority: true }],
+  ['another cluster with its member id', undefined, namesake(), {}],
   ['an unrelated cluster', 'avoid', alone('m1'), SINGLE],
   ['a cluster that it does not list', undefined, alone('m2'), SINGLE],
   ['a new node', undefined, ours('m1', { identity: undefined, members: [] }), SINGLE],

@@ -6,9 +6,15 @@
  */
 
 import type { NodeReport } from '../reports.ts'
-import { isOfOwnCluster, refuse, type AdmissionFacts, type Verdict } from './facts.ts'
+import {
+  isOfOtherCluster,
+  isOfOwnCluster,
+  refuse,
+  type AdmissionFacts,
+  type Verdict,
+} from './facts.ts'
 
-type CopyFacts = Pick<AdmissionFacts, 'member' | 'folder' | 'nodes'>
+type CopyFacts = Pick<AdmissionFacts, 'own' | 'member' | 'folder' | 'nodes'>
 
 /** Another node runs the member of this folder, whatever the ids and the zones of the two nodes. */
 export function copiedFolder(facts: CopyFacts): Verdict | undefined {
@@ -53,7 +59,14 @@ export function toDetach(folder: string): string {
   return `run "rollcall members detach --data ${folder}"`
 }
 
-function withOwnMember({ member, nodes }: CopyFacts): NodeReport[] {
+/**
+ * A member id is unique only within its cluster. etcd derives it from the member's URL and the second
+ * of its join, and two Kubernetes clusters may give their pods the same names.
+ */
+function withOwnMember({ own, member, nodes }: CopyFacts): NodeReport[] {
   const memberId = member?.memberId
-  return memberId === undefined ? [] : nodes.filter((other) => other.member?.memberId === memberId)
+  if (memberId === undefined) return []
+  return nodes.filter(
+    (other) => other.member?.memberId === memberId && !isOfOtherCluster(other, own),
+  )
 }
