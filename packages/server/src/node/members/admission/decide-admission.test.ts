@@ -13,7 +13,12 @@ const younger = { identity: { token: 'young', foundedAtMs: 3_000 } }
 const DETACH = '"rollcall members detach --data /data"'
 const west = { zone: 'west' }
 const namesake = (more: Partial<NodeReport> = {}) =>
-  theirs('n1', { address: 'west:1', ...west, member: original().member, ...more })
+  theirs('n1', {
+    ...west,
+    address: 'west:1',
+    member: member('running', { memberId: 'a1', url: 'http://own:1' }),
+    ...more,
+  })
 const alone = (node: string) => theirs(node, { members: [node] })
 const RECOVERED = { own: { members: ['n1'], data: { recoveredAtMs: 5 } } }
 const recoveredAt = (at: number) => ({ member: member('running', { recoveredAt: at }) })
@@ -32,7 +37,10 @@ test.each<[string, NodeReport[], Situation]>([
   [DETACH, [original()], { own: { id: 'renamed' } }],
   ['is a copy of', [original(west), ours('n2', west), ours('n3', west)], {}],
   ['is a copy of', [original(), ours('n2'), ours('n3')], RECOVERED],
-  ['is a copy of', [original({ identity: undefined })], {}],
+  ['is a copy of', [namesake({ identity: undefined })], {}],
+  ['is a copy of', [namesake({ identity: original().identity })], {}],
+  ['is a copy of', [namesake({ zone: 'east' })], {}],
+  ['is a copy of', [namesake({ member: original().member })], {}],
   [`for staging, run ${DETACH}`, [ours('n1')], {}],
   ['use an empty folder', [ours('n1')], { own: { data: undefined }, member: undefined }],
   ['which --join names', [alone('m1')], SINGLE],
@@ -85,7 +93,6 @@ test.each<[string, NodeReport[], Situation]>([
   ['neither node has a member', [ours('n4', { member: undefined })], { member: undefined }],
   ['a linked zone uses its id', [theirs('n1', west)], { join: [], peers: ['n1:1'] }],
   ['a linked zone uses its member id', [ours('n2'), namesake()], { peers: ['west:1'] }],
-  ['an unlisted cluster uses its member id', [namesake({ zone: 'east' })], {}],
   ['an unlisted cluster uses its id', [theirs('n1', { address: 'n2:1' })], { join: [] }],
   ['two single nodes have met before', [alone('m1')], { ...SINGLE, remembered: ['m1:1'] }],
   ['it does not know its members', [alone('m1')], { ...SINGLE, own: { members: [] } }],
@@ -123,7 +130,7 @@ test.each<[string, string | undefined, NodeReport, Situation]>([
   ['its original, which has started first', 'refuse', original(), { hasMajority: true }],
   ['a copy that has started later', 'avoid', original(later), { hasMajority: true }],
   ['a copy without a majority', 'avoid', original({ hasLeader: false }), { hasMajority: true }],
-  ['another cluster with its member id', undefined, namesake(), {}],
+  ['another site with its member id', undefined, namesake({ node: 'x' }), {}],
   ['an unrelated cluster', 'avoid', alone('m1'), SINGLE],
   ['a cluster that it does not list', undefined, alone('m2'), SINGLE],
   ['a new node', undefined, ours('m1', { identity: undefined, members: [] }), SINGLE],

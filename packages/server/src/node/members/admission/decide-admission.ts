@@ -5,7 +5,7 @@
  * @module
  */
 
-import { copiedFolder, duplicateId, duplicateMember } from './duplicates.ts'
+import { copiedFolder, duplicateId, duplicateMember, withoutNamesakes } from './duplicates.ts'
 import type { AdmissionFacts, Verdict } from './facts.ts'
 import { outrankedCatalog, replacedCluster } from './other-catalogs.ts'
 import { divergedRecovery, missedRecovery } from './recoveries.ts'
@@ -29,7 +29,7 @@ type Case = (facts: AdmissionFacts) => Verdict | undefined
 
 /** The first case that applies decides. A copy comes first, since any other advice would mislead. */
 const CASES: readonly (readonly [Moment, Case])[] = [
-  ['start', copiedFolder],
+  ['start', (facts) => copiedFolder(withoutNamesakes(facts))],
   ['start', duplicateId],
   ['start', wrongZone],
   ['start', joinsOtherZone],

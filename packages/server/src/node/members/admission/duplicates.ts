@@ -14,7 +14,7 @@ import {
   type Verdict,
 } from './facts.ts'
 
-type CopyFacts = Pick<AdmissionFacts, 'own' | 'member' | 'folder' | 'nodes'>
+type CopyFacts = Pick<AdmissionFacts, 'member' | 'folder' | 'nodes'>
 
 /** Another node runs the member of this folder, whatever the ids and the zones of the two nodes. */
 export function copiedFolder(facts: CopyFacts): Verdict | undefined {
@@ -44,7 +44,7 @@ export function duplicateId({ own, config, folder, nodes }: AdmissionFacts): Ver
 export function duplicateMember(facts: AdmissionFacts): Verdict | undefined {
   const { own, member, hasMajority, startedAtMs } = facts
   // The port of this node is open by now, so one of the answers may be its own.
-  const other = withOwnMember(facts).find(
+  const other = withOwnMember(withoutNamesakes(facts)).find(
     (one) => one.node !== own.id || one.member?.url !== member?.url,
   )
   if (!other) return undefined
@@ -54,19 +54,24 @@ export function duplicateMember(facts: AdmissionFacts): Verdict | undefined {
   return { kind: 'avoid', reason }
 }
 
+/**
+ * Omits the nodes of other sites that may have the id of this member by chance. etcd derives the id
+ * from the raft address and the second of the join, and two Kubernetes clusters may use the same
+ * addresses. Another token alone proves nothing, since a new `--etcd-prefix` changes it too.
+ */
+export function withoutNamesakes(facts: AdmissionFacts): AdmissionFacts {
+  const { own, config, member, nodes } = facts
+  const isNamesake = (other: NodeReport): boolean =>
+    other.zone !== config.zone && isOfOtherCluster(other, own) && other.member?.url === member?.url
+  return { ...facts, nodes: nodes.filter((other) => !isNamesake(other)) }
+}
+
 /** Returns the advice that separates a copied folder from its cluster. */
 export function toDetach(folder: string): string {
   return `run "rollcall members detach --data ${folder}"`
 }
 
-/**
- * A member id is unique only within its cluster. etcd derives it from the member's URL and the second
- * of its join, and two Kubernetes clusters may give their pods the same names.
- */
-function withOwnMember({ own, member, nodes }: CopyFacts): NodeReport[] {
+function withOwnMember({ member, nodes }: CopyFacts): NodeReport[] {
   const memberId = member?.memberId
-  if (memberId === undefined) return []
-  return nodes.filter(
-    (other) => other.member?.memberId === memberId && !isOfOtherCluster(other, own),
-  )
+  return memberId === undefined ? [] : nodes.filter((other) => other.member?.memberId === memberId)
 }
