@@ -93,6 +93,8 @@ test.each<[string, NodeReport[], Situation]>([
   ['neither node has a member', [ours('n4', { member: undefined })], { member: undefined }],
   ['a linked zone uses its id', [theirs('n1', west)], { join: [], peers: ['n1:1'] }],
   ['a linked zone uses its member id', [ours('n2'), namesake()], { peers: ['west:1'] }],
+  ['a node of a linked zone has no member', [namesake({ member: undefined })], {}],
+  ['it links a zone, and has no member', [namesake()], { member: undefined }],
   ['an unlisted cluster uses its id', [theirs('n1', { address: 'n2:1' })], { join: [] }],
   ['two single nodes have met before', [alone('m1')], { ...SINGLE, remembered: ['m1:1'] }],
   ['it does not know its members', [alone('m1')], { ...SINGLE, own: { members: [] } }],
