@@ -208,7 +208,8 @@ async function checkToken(
     try {
       if (await queue.isFirst(token, signal)) continue
       const { kind, name } = queue
-      const message = `This process has lost the ${kind} "${name}": it left the queue, or a backup was restored. Stop what depends on it.`
+      // This check may notice a revoked lease before the next renewal does.
+      const message = `This process has lost the ${kind} "${name}": its lease has ended, it left the queue, or a backup was restored. Stop what depends on it.`
       lost.abort(new RegistryError('not_holder', message, { details: { name, token } }))
       return
     } catch (error) {

@@ -148,6 +148,25 @@ test('aborts the work if the lock was released although the lease lives', async 
   expect(revoked).toEqual([7])
 })
 
+test('names the lease as a cause if it is revoked between a renewal and the check of the token', async () => {
+  const { clock, far, run } = setUp()
+  const renewedAtMs: number[] = []
+  far.keepAlive = async () => {
+    renewedAtMs.push(clock.monotonicMs())
+    far.keepAlive = () => Promise.reject(new RegistryError('lease_not_found', 'No.'))
+    far.isCurrent = false
+    return { id: 7, ttlMs: TTL_MS }
+  }
+  const lost = errorOf(run(untilAborted(clock).work))
+  await clock.advance(0)
+  await clock.advance(TTL_MS / 3)
+  expect(renewedAtMs).toHaveLength(1)
+  expect(await lost).toMatchObject({
+    code: 'not_holder',
+    message: expect.stringContaining('the lock "job": its lease has ended, it left the queue, or'),
+  })
+})
+
 test('the signal of the caller ends the wait, or the work with its result', async () => {
   const { clock, far, revoked, run } = setUp()
   const stop = new AbortController()

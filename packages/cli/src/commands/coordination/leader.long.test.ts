@@ -66,7 +66,10 @@ test('stops the command when the lead is lost, and campaigns again', async () =>
   await s.untilOutput('up;stopped;up')
   running.signal('SIGTERM')
   expect(await running.code).toBe(0)
-  expect(running.err).toEqual([expect.stringMatching(/^Not the leader, campaigning again: Lease /)])
+  // A renewal or a check of the token notices the loss, whichever is due first.
+  const loss =
+    /^Not the leader, campaigning again: (?:Lease \d+ is lost: it|.+: its lease) has ended/
+  expect(running.err).toEqual([expect.stringMatching(loss)])
 })
 
 test('lets another machine run a command that fails, and campaigns again', async () => {

@@ -78,5 +78,6 @@ test('stops the command when the lock is lost', async () => {
   await s.run(['lease', 'revoke', String(lock?.lease)])
   expect(await running.code).toBe(1)
   expect(await s.output()).toBe('up;SIGTERM;')
-  expect(running.err.at(-1)).toMatch(/^Lease \d+ is lost: /)
+  // A renewal or a check of the token notices the loss, whichever is due first.
+  expect(running.err.at(-1)).toMatch(/^Lease \d+ is lost: it has ended|"job": its lease has ended/)
 })
