@@ -81,7 +81,7 @@ export class CommandRun implements Disposable {
   readonly #hurry = (): void => {
     this.#terminate()
     const leftMs = (this.#options.held?.marginMs ?? 0) - KILL_TAKES_MS
-    const reason = `Its lease is lost, which left ${formatDuration(Math.round(leftMs))} to stop. A longer --ttl gives more time.`
+    const reason = `It has lost what it held, and had ${formatDuration(Math.round(leftMs))} to stop. A longer --ttl gives more time.`
     this.#killIn(leftMs, reason)
   }
 

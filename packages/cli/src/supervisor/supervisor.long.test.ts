@@ -116,7 +116,7 @@ test('the margin ends a longer grace that has begun', async () => {
   lost.abort()
   await exit
   expect(await s.running()).toBe(0)
-  expect(s.warnings).toEqual([expect.stringMatching(/Its lease is lost, which left 100 ms/)])
+  expect(s.warnings).toEqual([expect.stringMatching(/has lost what it held, and had 100 ms/)])
 })
 
 test('stopping one command leaves the others alone, and so does its "kill 0"', async () => {
