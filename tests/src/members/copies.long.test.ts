@@ -57,4 +57,28 @@ test('a copy stays away from its cluster, and becomes a separate cluster when it
   const [copy, original] = [await nodes.untilVoters('copy', 1), await nodes.untilVoters('n1', 2)]
   expect([copy.instances.members, original.instances.members]).toEqual([1, 2])
   expect(copy.catalog?.clusterToken).not.toBe(original.catalog?.clusterToken)
+  const clusterIdOf = (id: string) =>
+    until(`${id} reports its cluster id`, async () => {
+      const { catalog } = await nodes.untilVoters(id, id === 'copy' ? 1 : 2)
+      return catalog?.member?.clusterId
+    })
+  expect(await clusterIdOf('n2')).toBe(await clusterIdOf('n1'))
+  expect(await clusterIdOf('copy')).not.toBe(await clusterIdOf('n1'))
+})
+
+test('a copy in another site stays away from an original that has changed its prefix', async () => {
+  await using nodes = new MemberNodes()
+  await nodes.startAll(IDS)
+  await untilFormed(nodes)
+  await nodes.stopAll(IDS)
+  const join = await nodes.listOf(['copy'])
+  await copyDataFolder(nodes.dataOf('n2'), nodes.dataOf('copy'))
+  await Promise.all(
+    IDS.map(async (id) =>
+      nodes.start(id, { join: await nodes.listOf(IDS), args: ['--etcd-prefix', '/other'] }),
+    ),
+  )
+  await untilFormed(nodes)
+  const args = ['--zone', 'staging', '--peers', await nodes.listOf(['n2'])]
+  await expect(nodes.start('copy', { join, args })).rejects.toThrow('is a copy of')
 })

@@ -77,6 +77,9 @@ export const OwnMemberView = Type.Object({
   copy: Type.Optional(CatalogCopy),
   url: Field.String('The URL at which other members reach this member.'),
   memberId: Optional.String('Hexadecimal, as in etcdctl.'),
+  clusterId: Optional.String(
+    "The id of the member's cluster in etcd, hexadecimal. Absent until the member has had a leader with release 0.9.0 or later.",
+  ),
   revision: Optional.Integer(
     'The revision up to which the member has all writes. It is known even without a majority.',
   ),

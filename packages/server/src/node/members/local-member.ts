@@ -6,7 +6,7 @@
  * @module
  */
 
-import { hasCode, invalidArgument, type OwnMemberView } from '@rollcall/protocol'
+import { hasCode, invalidArgument, present, type OwnMemberView } from '@rollcall/protocol'
 import { together, withoutRepeats, type Logger, type Surroundings } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
 import {
@@ -168,11 +168,12 @@ export class LocalMember {
       ...(activity?.kind === 'copying' && { copy: activity.copy }),
     }
     if (state === 'empty') return { ...view, ...this.#entry.intent }
-    const { ID, base = 0, recoveredAtMs = 0 } = this.#own.value ?? {}
+    const { ID, clusterId, base = 0, recoveredAtMs = 0 } = this.#own.value ?? {}
     const { revision } = this.#facts ?? {}
     return {
       ...view,
       ...(ID !== undefined && { memberId: formatMemberId(ID) }),
+      ...(clusterId !== undefined && { clusterId: formatMemberId(clusterId) }),
       ...(revision !== undefined && { revision: base + revision }),
       ...(this.keeper.isLastCopy && { isLastCopy: true }),
       ...(recoveredAtMs > 0 && { recoveredAt: recoveredAtMs }),
@@ -220,7 +221,7 @@ export class LocalMember {
     return new Map(moved)
   }
 
-  async #settle({ id: ID, members }: MemberFacts, look: MemberLook): Promise<void> {
+  async #settle({ id: ID, clusterId, members }: MemberFacts, look: MemberLook): Promise<void> {
     const { config, membership, onEntered } = this.#options
     const own = members.find((member) => member.ID === ID)
     if (!own || (own.isLearner && !this.#integrity.mayVote)) return
@@ -230,6 +231,7 @@ export class LocalMember {
       ...before,
       ID: own.ID,
       node: config.id,
+      ...present({ clusterId }),
       isLearner: false,
     }))
     const isNamed = this.#mayBeNamed(members)

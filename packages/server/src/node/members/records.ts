@@ -48,6 +48,8 @@ const MemberRecord = Type.Partial(
     /** The id of the member in etcd, and the id of its node. */
     ID: Type.String(),
     node: Type.String(),
+    /** The id of its cluster in etcd. Releases before 0.9.0 do not store it. */
+    clusterId: Type.String(),
     /** See `MemberHistory`. */
     base: Type.Integer(),
     recoveredAtMs: Type.Integer(),

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { TTL_MAX_MS } from '../../../catalog/engine/lease-terms.ts'
 import { etcdSecondsOf, leaseTimeOf, ttlMsOf } from './lease-margin.ts'
 
-const header = { member_id: '7', revision: '1', raft_term: '2' }
+const header = { cluster_id: '1', member_id: '7', revision: '1', raft_term: '2' }
 const answer = (granted: number, left: number) => ({
   header,
   ID: '1',

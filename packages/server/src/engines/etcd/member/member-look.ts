@@ -25,6 +25,7 @@ export interface MemberLookOptions {
 /** A value is undefined if the member does not report it now. */
 export interface MemberFacts {
   readonly id: string | undefined
+  readonly clusterId: string | undefined
   /** Without a leader, a member accepts connections, and answers nothing that other nodes need. */
   readonly hasLeader: boolean
   /** The etcd revision up to which the member has applied writes. */
@@ -48,6 +49,7 @@ export class MemberLook implements Disposable {
     const status = await unlessFailed(this.#member.ask(METHODS.status, {}))
     return {
       id: status?.header?.member_id,
+      clusterId: status?.header?.cluster_id,
       hasLeader: status !== undefined && status.leader !== NO_LEADER,
       revision: status ? Number(status.header?.revision) : await revisionAt(at(METRICS_NAME)),
       members: (await membersAt(at(PEER_NAME))) ?? [],

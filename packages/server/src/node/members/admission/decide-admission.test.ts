@@ -12,13 +12,18 @@ const SINGLE = { own: { members: ['n1'] }, remembered: [], join: ['n1:1', 'm1:1'
 const younger = { identity: { token: 'young', foundedAtMs: 3_000 } }
 const DETACH = '"rollcall members detach --data /data"'
 const west = { zone: 'west' }
+const inCluster = (clusterId: string) => ({
+  member: member('running', { memberId: 'a1', clusterId }),
+})
 const namesake = (more: Partial<NodeReport> = {}) =>
   theirs('n1', {
     ...west,
     address: 'west:1',
-    member: member('running', { memberId: 'a1', url: 'http://own:1' }),
+    ...inCluster('c2'),
     ...more,
   })
+const BY_CHANCE = 'If it is not a copy, the ids are equal by chance'
+const ofOldRelease = { member: member('running', { memberId: 'a1' }) }
 const alone = (node: string) => theirs(node, { members: [node] })
 const RECOVERED = { own: { members: ['n1'], data: { recoveredAtMs: 5 } } }
 const recoveredAt = (at: number) => ({ member: member('running', { recoveredAt: at }) })
@@ -37,10 +42,13 @@ test.each<[string, NodeReport[], Situation]>([
   [DETACH, [original()], { own: { id: 'renamed' } }],
   ['is a copy of', [original(west), ours('n2', west), ours('n3', west)], {}],
   ['is a copy of', [original(), ours('n2'), ours('n3')], RECOVERED],
-  ['is a copy of', [namesake({ identity: undefined })], {}],
-  ['is a copy of', [namesake({ identity: original().identity })], {}],
-  ['is a copy of', [namesake({ zone: 'east' })], {}],
-  ['is a copy of', [namesake({ member: original().member })], {}],
+  ['is a copy of', [namesake(inCluster('c1'))], {}],
+  ['is a copy of', [namesake({ ...ofOldRelease, identity: undefined })], {}],
+  ['is a copy of', [namesake({ ...ofOldRelease, zone: 'east' })], {}],
+  ['is a copy of', [namesake(ofOldRelease), original()], {}],
+  [BY_CHANCE, [namesake(ofOldRelease)], {}],
+  [BY_CHANCE, [namesake()], ofOldRelease],
+  ['which --peers names', [namesake({ zone: 'east', node: 'm1' })], { peers: ['west:1'] }],
   [`for staging, run ${DETACH}`, [ours('n1')], {}],
   ['use an empty folder', [ours('n1')], { own: { data: undefined }, member: undefined }],
   ['which --join names', [alone('m1')], SINGLE],

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { copiedFolder, duplicateId, duplicateMember, withoutNamesakes } from './duplicates.ts'
+import { copiedFolder, duplicateId, duplicateMember, possibleCopy } from './duplicates.ts'
 import type { AdmissionFacts, Verdict } from './facts.ts'
 import { outrankedCatalog, replacedCluster } from './other-catalogs.ts'
 import { divergedRecovery, missedRecovery } from './recoveries.ts'
@@ -29,7 +29,8 @@ type Case = (facts: AdmissionFacts) => Verdict | undefined
 
 /** The first case that applies decides. A copy comes first, since any other advice would mislead. */
 const CASES: readonly (readonly [Moment, Case])[] = [
-  ['start', (facts) => copiedFolder(withoutNamesakes(facts))],
+  ['start', possibleCopy],
+  ['start', copiedFolder],
   ['start', duplicateId],
   ['start', wrongZone],
   ['start', joinsOtherZone],

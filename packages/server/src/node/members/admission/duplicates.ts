@@ -16,6 +16,24 @@ import {
 
 type CopyFacts = Pick<AdmissionFacts, 'member' | 'folder' | 'nodes'>
 
+/**
+ * A node of another site has the id of this member, and one of the two does not know its cluster id.
+ * Their tokens differ, but a new `--etcd-prefix` also gives an original another token than its copy.
+ */
+export function possibleCopy(facts: AdmissionFacts): Verdict | undefined {
+  const { own, config, member, folder } = facts
+  const isDoubtful = (other: NodeReport): boolean =>
+    other.zone !== config.zone &&
+    isOfOtherCluster(other, own) &&
+    (other.member?.clusterId === undefined || member?.clusterId === undefined)
+  const others = withOwnMember(facts)
+  const [first] = others
+  if (!first || !others.every(isDoubtful)) return undefined
+  return refuse(
+    `The data folder "${folder}" has the same member id as the running node "${first.node}" of site "${first.zone}" at ${first.address}. If the folder is a copy for a drill or for staging, ${toDetach(folder)}. If it is not a copy, the ids are equal by chance: start this node without --peers until both nodes have run release 0.9.0 or later.`,
+  )
+}
+
 /** Another node runs the member of this folder, whatever the ids and the zones of the two nodes. */
 export function copiedFolder(facts: CopyFacts): Verdict | undefined {
   const [original] = withOwnMember(facts)
@@ -44,7 +62,7 @@ export function duplicateId({ own, config, folder, nodes }: AdmissionFacts): Ver
 export function duplicateMember(facts: AdmissionFacts): Verdict | undefined {
   const { own, member, hasMajority, startedAtMs } = facts
   // The port of this node is open by now, so one of the answers may be its own.
-  const other = withOwnMember(withoutNamesakes(facts)).find(
+  const other = withOwnMember(facts).find(
     (one) => one.node !== own.id || one.member?.url !== member?.url,
   )
   if (!other) return undefined
@@ -54,24 +72,23 @@ export function duplicateMember(facts: AdmissionFacts): Verdict | undefined {
   return { kind: 'avoid', reason }
 }
 
-/**
- * Omits the nodes of other sites that may have the id of this member by chance. etcd derives the id
- * from the raft address and the second of the join, and two Kubernetes clusters may use the same
- * addresses. Another token alone proves nothing, since a new `--etcd-prefix` changes it too.
- */
-export function withoutNamesakes(facts: AdmissionFacts): AdmissionFacts {
-  const { own, config, member, nodes } = facts
-  const isNamesake = (other: NodeReport): boolean =>
-    other.zone !== config.zone && isOfOtherCluster(other, own) && other.member?.url === member?.url
-  return { ...facts, nodes: nodes.filter((other) => !isNamesake(other)) }
-}
-
 /** Returns the advice that separates a copied folder from its cluster. */
 export function toDetach(folder: string): string {
   return `run "rollcall members detach --data ${folder}"`
 }
 
+/**
+ * The member id alone proves nothing. etcd derives it from the raft address and the second of the
+ * join, and two Kubernetes clusters may use the same addresses.
+ */
 function withOwnMember({ member, nodes }: CopyFacts): NodeReport[] {
-  const memberId = member?.memberId
-  return memberId === undefined ? [] : nodes.filter((other) => other.member?.memberId === memberId)
+  const { memberId, clusterId } = member ?? {}
+  if (memberId === undefined) return []
+  return nodes.filter(
+    ({ member: other }) => other?.memberId === memberId && mayBeEqual(other.clusterId, clusterId),
+  )
+}
+
+function mayBeEqual(one: string | undefined, other: string | undefined): boolean {
+  return one === undefined || other === undefined || one === other
 }

@@ -40,7 +40,7 @@ export function factsWith(nodes: readonly NodeReport[], situation: Situation = {
   const { own, join = LIST, peers = [], ...more } = situation
   return {
     own: { id: 'n1', identity: OWN, members: ALL, data: { recoveredAtMs: 0 }, ...own },
-    member: member('starting', { memberId: 'a1', url: 'http://own:1' }),
+    member: member('starting', { memberId: 'a1', clusterId: 'c1', url: 'http://own:1' }),
     startedAtMs: 5_000,
     hasMajority: false,
     config: { zone: 'east', join, peers },
