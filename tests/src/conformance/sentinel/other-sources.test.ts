@@ -4,11 +4,14 @@
  */
 
 import type { SentinelApp, SentinelHeldRules } from '@rollcall/protocol'
+import { systemClock } from '@rollcall/runtime'
 import { until } from '@rollcall/runtime/testing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Site, type Shop } from './site.ts'
 
 const TWO_HEARTBEATS = { timeout: 30_000, interval: 500 }
+/** A shop waits 1,100 ms before its calls. Sentinel's window moves on in steps of 500 ms. */
+const ONE_WINDOW_MS = 1_100 + 500
 const SHARED = { resource: 'pay', count: 10, clusterMode: true }
 const RULE = { ...SHARED, clusterConfig: { flowId: 7, thresholdType: 1 } }
 
@@ -21,10 +24,13 @@ const notices = async () => (await stateOf('shop')).notices?.map(({ message }) =
 const saysSoon = async (text: string) => {
   await expect.poll(notices, TWO_HEARTBEATS).toEqual([expect.stringContaining(text)])
 }
-const passedOnBoth = async () => {
-  const [one, other] = await Promise.all([first.passed('pay'), second.passed('pay')])
-  return one + other
-}
+/** Repeats calls that were too slow for one window, as the first calls to a token server can be. */
+const passedOnBoth = () =>
+  until('all calls fall into one window', async () => {
+    const startMs = systemClock.monotonicMs()
+    const [one, other] = await Promise.all([first.passed('pay'), second.passed('pay')])
+    return systemClock.monotonicMs() - startMs < ONE_WINDOW_MS ? one + other : undefined
+  })
 
 beforeAll(async () => {
   site = await Site.open()
