@@ -200,7 +200,8 @@ interface Limit {
 
 function texts(list: Limit, item: Limit, all?: Limit): Fact<readonly string[]> {
   return fact<readonly string[]>({
-    absent: Object.freeze([]),
+    // Not frozen: on Node.js 26, `JSON.stringify` takes twice as long for a record with a frozen array.
+    absent: [],
     check: (values) => {
       checkLimit(list.what, list.max, values.length)
       for (const { length } of values) checkLimit(item.what, item.max, length)
