@@ -10,7 +10,7 @@ import type { EngineCluster } from '../../catalog/engine.ts'
 import { asRefusal, engineFull, EtcdFailure } from './client/etcd-failure.ts'
 import type { EtcdMember, MemberStatus } from './client/messages.ts'
 import type { EtcdParts } from './local-state.ts'
-import { formatMemberId } from './member-probes.ts'
+import { formatEtcdId } from './member-probes.ts'
 import { METHODS } from './client/methods.ts'
 import { isSoundVersion } from './sound-version.ts'
 
@@ -159,7 +159,7 @@ function shownBy(status: MemberStatus | undefined): Omit<MemberReport, 'members'
   const quotaBytes = Number(dbSizeQuota) > 0 ? Number(dbSizeQuota) : undefined
   return {
     version,
-    leader: leader === NO_LEADER ? undefined : formatMemberId(leader),
+    leader: leader === NO_LEADER ? undefined : formatEtcdId(leader),
     sizeBytes: Number(dbSize),
     quotaBytes,
     freeBytes: quotaBytes && Math.max(0, quotaBytes - Number(dbSizeInUse)),

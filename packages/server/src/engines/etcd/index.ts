@@ -16,7 +16,7 @@ export { PeerFlagRepair } from './member/changes/peer-flag-repair.ts'
 export { isRunningAt } from './member/raft-api.ts'
 export { recoverCatalog, moveCatalog } from './member/move-catalog.ts'
 export { readChangesSince, type ContentChanges } from './member/content-changes.ts'
-export { formatMemberId } from './member-probes.ts'
+export { formatEtcdId } from './member-probes.ts'
 export type { EtcdMember } from './client/messages.ts'
 export {
   readCluster,

@@ -98,7 +98,7 @@ export function presentMember(
   state: EngineMember['state'],
 ): EngineMember {
   const address = (peerURLs[0] ?? '').replace(/^https?:\/\//, '')
-  return { id: formatMemberId(ID), name, address, hasVote: !isLearner, state }
+  return { id: formatEtcdId(ID), name, address, hasVote: !isLearner, state }
 }
 
 /**
@@ -120,7 +120,7 @@ function isUsable(url: string): boolean {
   return /^https?:/.test(url) && URL.canParse(url)
 }
 
-/** Formats the id of a member as etcd's own tools do. */
-export function formatMemberId(id: string): string {
+/** Formats the id of a member or a cluster as etcd's own tools do. */
+export function formatEtcdId(id: string): string {
   return BigInt(id).toString(16)
 }

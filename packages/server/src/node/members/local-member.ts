@@ -15,7 +15,7 @@ import {
   hasStableName,
   MemberLook,
   PeerFlagRepair,
-  formatMemberId,
+  formatEtcdId,
   type AnyMember,
   type OwnMember,
   type MemberHistory,
@@ -135,7 +135,7 @@ export class LocalMember {
   get problem(): string | undefined {
     const { members, view } = this
     const own = members.find(
-      ({ ID, name }) => formatMemberId(ID) === view.memberId || name === this.#options.config.id,
+      ({ ID, name }) => formatEtcdId(ID) === view.memberId || name === this.#options.config.id,
     )
     const isStranded = own && !own.peerURLs.includes(view.url) && !members.some(hasStableName)
     if (this.hasLeader || !isStranded) return this.keeper.problem
@@ -172,8 +172,8 @@ export class LocalMember {
     const { revision } = this.#facts ?? {}
     return {
       ...view,
-      ...(ID !== undefined && { memberId: formatMemberId(ID) }),
-      ...(clusterId !== undefined && { clusterId: formatMemberId(clusterId) }),
+      ...(ID !== undefined && { memberId: formatEtcdId(ID) }),
+      ...(clusterId !== undefined && { clusterId: formatEtcdId(clusterId) }),
       ...(revision !== undefined && { revision: base + revision }),
       ...(this.keeper.isLastCopy && { isLastCopy: true }),
       ...(recoveredAtMs > 0 && { recoveredAt: recoveredAtMs }),
@@ -212,11 +212,9 @@ export class LocalMember {
   /** Returns the current addresses of the members that this member knows at an outdated address. */
   #moved(members: readonly EtcdMember[]): Map<string, string> {
     const moved = this.#options.neighbours.reports.flatMap(({ member: other }) => {
-      const known = members.find(({ ID }) => formatMemberId(ID) === other?.memberId)
+      const known = members.find(({ ID }) => formatEtcdId(ID) === other?.memberId)
       if (!other || !known || known.peerURLs.includes(other.url)) return []
-      return [
-        [stableName(formatMemberId(known.ID)), other.url.replace(/^https?:\/\//, '')] as const,
-      ]
+      return [[stableName(formatEtcdId(known.ID)), other.url.replace(/^https?:\/\//, '')] as const]
     })
     return new Map(moved)
   }

@@ -16,7 +16,7 @@ import type { Config } from '../../config/index.ts'
 import {
   AnyMember,
   Membership,
-  formatMemberId,
+  formatEtcdId,
   readHistory,
   OwnMember,
   unlessFailed,
@@ -249,7 +249,7 @@ export class MemberCatalog implements Actor, AsyncDisposable {
     const own = this.local?.view
     // etcd uses this member's own list, and exits for good if that list gives it no vote.
     const voters = (this.local?.members ?? []).flatMap(({ ID, name, isLearner }) => {
-      return isLearner ? [] : formatMemberId(ID) === own?.memberId ? id : name
+      return isLearner ? [] : formatEtcdId(ID) === own?.memberId ? id : name
     })
     const others = this.#members.filter(({ name }) => name !== id)
     const rejecting = await rejectingVoters(this.#rejecting, others)

@@ -7,7 +7,7 @@
 import type { OwnMemberView } from '@rollcall/protocol'
 import type { Clock } from '@rollcall/runtime'
 import type { Config } from '../../config/index.ts'
-import { formatMemberId, isRunningAt, type EtcdMember } from '../../engines/etcd/index.ts'
+import { formatEtcdId, isRunningAt, type EtcdMember } from '../../engines/etcd/index.ts'
 import type { ClusterView } from '../../operations/cluster-view.ts'
 import type { MemberStatus } from '../../instances/index.ts'
 import type { NodeCertificate } from '../../security/index.ts'
@@ -169,7 +169,7 @@ export class OtherNodes {
     const { reports } = await this.ask()
     const isReported = reports.some(
       ({ member: other }) =>
-        other?.memberId === formatMemberId(member.ID) && other.state !== 'removed',
+        other?.memberId === formatEtcdId(member.ID) && other.state !== 'removed',
     )
     return isReported || (await isRunningAt(member, { tls }))
   }
@@ -182,7 +182,7 @@ export class OtherNodes {
   async isAvailable(member: EtcdMember, own: OwnMemberView | undefined): Promise<boolean> {
     if (await isRunningAt(member, { tls: this.#options.certificate })) return true
     const views = own ? [own] : (await this.ask()).reports.map((report) => report.member)
-    const view = views.find((one) => one?.memberId === formatMemberId(member.ID))
+    const view = views.find((one) => one?.memberId === formatEtcdId(member.ID))
     // A member that hangs is still `running`, but reports no revision.
     return view?.state === 'running' && view.revision !== undefined
   }

@@ -14,7 +14,7 @@
 
 import { asRefusal } from '../client/etcd-failure.ts'
 import type { EtcdMember } from '../client/messages.ts'
-import { formatMemberId } from '../member-probes.ts'
+import { formatEtcdId } from '../member-probes.ts'
 import { METHODS, type Method } from '../client/methods.ts'
 import type { AnyMember } from './any-member.ts'
 import { lastVoter, refusalOf } from './changes/change-refusals.ts'
@@ -60,7 +60,7 @@ export function hasStableName({ ID, peerURLs }: EtcdMember): boolean {
 }
 
 function stableUrl(ID: string): string {
-  return `unix://${stableName(formatMemberId(ID))}`
+  return `unix://${stableName(formatEtcdId(ID))}`
 }
 
 export class Membership {

@@ -8,7 +8,7 @@
 import { RegistryError } from '@rollcall/protocol/errors'
 import type { EtcdMember } from '../../client/messages.ts'
 import { METHODS } from '../../client/methods.ts'
-import { formatMemberId } from '../../member-probes.ts'
+import { formatEtcdId } from '../../member-probes.ts'
 import type { Ask } from '../any-member.ts'
 import type { InitialMember } from '../etcd-arguments.ts'
 import { ChangeLock } from './change-lock.ts'
@@ -147,7 +147,7 @@ function admissionOf(
   { id, members }: { readonly id: string; readonly members: readonly EtcdMember[] },
 ): Admission {
   return {
-    memberId: formatMemberId(ID),
+    memberId: formatEtcdId(ID),
     initialCluster: members.flatMap((member) =>
       member.peerURLs.map((url) => ({ name: member.ID === ID ? id : member.name, url })),
     ),

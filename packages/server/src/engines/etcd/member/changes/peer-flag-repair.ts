@@ -10,7 +10,7 @@
  */
 
 import { untilAborted, withoutRepeats, type Actor, type ClockAndLog } from '@rollcall/runtime'
-import { formatMemberId } from '../../member-probes.ts'
+import { formatEtcdId } from '../../member-probes.ts'
 import { METRICS_NAME, PEER_NAME, socketUrl } from '../client-socket.ts'
 import type { OwnMember } from '../own-member.ts'
 import { bodyOf, headersOf, isRunningAt, membersAt, type RaftTls } from '../raft-api.ts'
@@ -53,7 +53,7 @@ export class PeerFlagRepair implements Actor {
     const metrics = (await bodyOf({ url: socketUrl(sockets, METRICS_NAME) }, '/metrics')) ?? ''
     const repairs = [...metrics.matchAll(CLEARED_FLAG)].map(async ([, ownId = '', peerId = '']) => {
       const members = await membersAt({ url: socketUrl(sockets, PEER_NAME) })
-      const peer = members?.find(({ ID }) => formatMemberId(ID) === peerId)
+      const peer = members?.find(({ ID }) => formatEtcdId(ID) === peerId)
       if (!peer || !(await isRunningAt(peer, { tls }))) return []
       return (await this.#resetStream(ownId, peerId)) ? [peer.name] : []
     })
