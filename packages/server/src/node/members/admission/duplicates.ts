@@ -30,7 +30,7 @@ export function possibleCopy(facts: AdmissionFacts): Verdict | undefined {
   const [first] = others
   if (!first || !others.every(isDoubtful)) return undefined
   return refuse(
-    `The data folder "${folder}" has the same member id as the running node "${first.node}" of site "${first.zone}" at ${first.address}. If the folder is a copy for a drill or for staging, ${toDetach(folder)}. If it is not a copy, the ids are equal by chance: start this node without --peers until both nodes run release 0.9.0 or later and show "catalog.member.clusterId" in GET /cluster.`,
+    `The data folder "${folder}" has the same member id as the running node "${first.node}" of site "${first.zone}" at ${first.address}. If the folder is a copy for a drill or for staging, ${toDetach(folder)}. If it is not a copy, the ids are equal by chance: start this node without --peers until both nodes run release 0.9.0 or later and show "catalog.member.clusterId" in GET /registry/v1/cluster.`,
   )
 }
 
